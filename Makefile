@@ -51,7 +51,7 @@ lint:
 LAWS ?= core/sim:NoForkAndNoFraming core/sim:ErasUnderChaos core/sim:ErasAndEpochs core/sim:EpochsUnderChaos \
   core/sim:TooManyTwins core/sim:CrashAtEvery core/sim:ChainStaysLive core/sim:FallbackErasCommit \
   core/sim:LatencyIsSix core/sim:MessagesPerBlock core/sim:Soak core/sim:SameSeed core/sim:ProviderFaults \
-  core/sim:HubsUnderChaos \
+  core/sim:HubsUnderChaos core/sim:TimedFaultsKeep \
   core/hotshot:SimulatorKillsMutants operator/vault:NoCrash avs/registry:ReplayUnderReorgs \
   avs/registry:FaultyProvider avs/poster:ExecutesJobsOnceInSimulation cmd/espresso:OperatorLifeCycle \
   internal/evidencesource/branches:SimulatedFork contracts:SimulatedForks

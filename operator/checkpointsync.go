@@ -99,6 +99,10 @@ func (n *Node) syncCheckpoint(ctx context.Context, a *registry.Anchor) error {
 	n.epochs.AdmitOnly(append(slices.Clone(members), self), sockets)
 	log := n.deps.Log.With().Uint64("height", uint64(a.Height)).Uint64("epoch", uint64(a.Epoch)).Logger()
 	log.Info().Msg("syncing from the latest checkpoint on Ethereum")
+	if report := n.deps.simulation.Syncing; report != nil {
+		report(true)
+		defer report(false)
+	}
 	group, running := errgroup.WithContext(ctx)
 	group.Go(func() error { return n.network.Run(running) })
 	group.Go(func() error { return n.epochs.FollowTopology(running) })

@@ -32,7 +32,7 @@ const (
 	// Without it, "n=4,mbit=10,entry=1,tx=16384;for=5,kB=1500;for=60;for=3,kB=600" rejects most of its last phase.
 	lastBlockTime = time.Second
 	// hubBlocks limits the pending transactions to this many blocks with hubs. Without it,
-	// TestWholeNodeSimulationPassesFloodsDuringAnOverload/LargeLeaves often fails.
+	// the simulation's scenario hubs-flood-with-large-leaves often fails.
 	hubBlocks = 8
 )
 

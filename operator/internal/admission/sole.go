@@ -25,7 +25,7 @@ const (
 
 // soleBacklog is the backlog of an operator that is a quorum alone. Whatever it orders is final immediately, so the
 // mempool does not show how much its peers still have to download. Ordered bytes therefore count until the uplink could
-// have delivered them. TestWholeNodeSimulationOfASoleMember fails without this. It is safe for concurrent use.
+// have delivered them. The simulation's scenario sole-member fails without this. It is safe for concurrent use.
 type soleBacklog struct {
 	mu       sync.Mutex
 	at       time.Time // When bytes was last updated.

@@ -64,7 +64,7 @@ const (
 	// copiesBurst is for sending a whole payload to every operator, instead of a share.
 	copiesBurst = 250 * time.Millisecond
 	// leafBurst is for the shares of one block that a hub sends to its leaves. Without it,
-	// TestWholeNodeSimulationPassesFloodsDuringAnOverload/LargeLeaves fails.
+	// the simulation's scenario hubs-flood-with-large-leaves fails.
 	leafBurst = 60 * time.Millisecond
 	// listBurst is for the copies of the lists that are not delivered yet. Without it, the 99th percentile of
 	// TestWideAreaFairFloodBenchmark/ReservedFair doubles.

@@ -15,7 +15,7 @@ import (
 
 const (
 	// These are the bounds of the number of free lists per second. The lower one can exceed the lists' share of the
-	// uplink. If it is 1, TestWholeNodeSimulationPassesFloodsDuringAnOverload/SlowAuthor sometimes fails.
+	// uplink. If it is 1, the simulation's scenario fair-flood-at-slow-author sometimes fails.
 	minListRate, maxListRate = 0.5, 1000 / fair.TickMs
 	// listBurst is the number of free lists that an operator may start at once.
 	listBurst = 8

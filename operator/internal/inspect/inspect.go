@@ -63,6 +63,7 @@ type Hooks struct {
 	Decryption func(*Node, *decryption.Config)
 
 	BeforeIndex func(context.Context, *types.Block) // Delays the indexing of a block, at the tip or in a gap.
+	Syncing     func(bool)                          // Reports the start and the end of a sync from a checkpoint.
 	BeforeClose func()                              // Runs when the node has stopped, while its store is still open.
 }
 

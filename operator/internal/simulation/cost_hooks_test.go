@@ -174,7 +174,12 @@ func socketCost(bytes int) time.Duration {
 }
 
 func (c *meteredConn) Write(b []byte) (int, error) {
-	c.m.send(c.closed, usage{CPU: socketCost(len(b)), Messages: 1})
+	const closeNotify = 24 // The size of TLS's last message, which libp2p sends while it holds a sync.Mutex.
+	if work := (usage{CPU: socketCost(len(b)), Messages: 1}); len(b) == closeNotify {
+		c.m.deferWork(work)
+	} else {
+		c.m.send(c.closed, work)
+	}
 	return c.simulatedConn.Write(b)
 }
 

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/espresso-avs/espresso/client"
@@ -19,7 +18,6 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/blobtest"
-	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
 
@@ -48,20 +46,11 @@ func (s *sim) supports(kind string) bool {
 		(kind != simFair && kind != simReserved || table.Protocol() >= fair.Protocol)
 }
 
-func (s *sim) newVerifier() *client.Verifier {
+func (s *simNetwork) newVerifier() *client.Verifier {
 	return client.Trust(s.start.Domain, s.start.Params, operatortest.OwnTable(s.start.Tables[0]))
 }
 
-// A node loses its disk in both seeds. The first one has a faulty author, and the second one turns hubs off.
-func TestWholeNodeSimulationPassesSeedsWithHubsAndBlobs(t *testing.T) {
-	runSimIfRequested(t)
-	testsize.FullOnly(t)
-	t.Parallel()
-	runSimSeeds(t, simFirstHubSeed+8, simFirstHubSeed+9)
-}
-
-// hasBlobsWithHubs reports whether a scenario with hubs has blobs. It draws no random number, and excludes the fixed
-// seeds that have found other faults, so that those keep their scenarios.
+// hasBlobsWithHubs reports whether a long scenario with hubs has blobs.
 func (g *simGenerator) hasBlobsWithHubs() bool { return g.Seed%16 >= 7 && g.Seed%16 <= 12 }
 
 // followBlobs starts the rollup that reads blobs.

@@ -52,10 +52,7 @@ func simContractCode() (code hexutil.Bytes) {
 
 func (e *simEthereum) startLightClient(members []committee.Member) {
 	start, light := &e.w.start, e.deployment.LightClient
-	start.Params = types.DefaultParams()
-	start.Params.EpochBlocks, start.Params.BeaconSteps = uint64(e.w.setup.epochBlocks), 100
-	start.Params.RootLag = simL1States + simL1Finality
-	start.Params.DADraws = cmp.Or(e.scenario.DADraws, start.Params.DADraws)
+	start.Params = e.params
 	table, err := committee.New(0, types.Hash{}, members)
 	e.w.must(err)
 	at := types.L1Ref{Number: 1, Hash: types.Hash(e.blocks[1].header.Hash())}
@@ -115,13 +112,13 @@ func (e *simEthereum) results(b *simL1State, function string, args []any) []any 
 	case "SNAPSHOT_BLOCKS":
 		return []any{big.NewInt(1)}
 	case "DEALLOCATION_DELAY", "minWithdrawalDelayBlocks":
-		return []any{uint32(e.scenario.window())}
+		return []any{uint32(e.window)}
 	case "LIGHT_CLIENT":
 		return []any{e.deployment.LightClient}
 	case "getSlasher":
 		return []any{e.deployment.Slasher}
 	case "epochAge":
-		return []any{true, uint64(1), 1 + e.scenario.window()/2}
+		return []any{true, uint64(1), 1 + e.window/2}
 	case "finalized":
 		return []any{uint64(b.checkpoint.Height), b.checkpoint.Block, uint64(b.checkpoint.Epoch), b.checkpoint.L1Block}
 	case "tableOf":
@@ -158,18 +155,22 @@ func (e *simEthereum) results(b *simL1State, function string, args []any) []any 
 
 // postCheckpoints does the job of an aggregator.
 func (s *sim) postCheckpoints() {
-	for e := s.ethereum; ; {
-		if s.sleepSeconds(max(1, s.scenario.Checkpoint)); s.active["no-checkpoints"] > 0 {
-			continue
+	for {
+		if s.sleepSeconds(max(1, s.scenario.Checkpoint)); s.active["no-checkpoints"] == 0 {
+			s.ethereum.postCheckpoint(s.height(), func(h types.Height) *types.Block { return s.blocks[h].Block })
 		}
-		e.change(func() {
-			tip := s.blocks[s.height()]
-			for epoch := types.Epoch(len(e.next.tables) - 2); s.start.Params.Root(epoch) <= tip.Height; epoch++ {
-				root := s.blocks[s.start.Params.Root(epoch)]
-				e.next.tables = append(e.next.tables, cmp.Or(root.Header.NextTable, e.next.tables[epoch+1]))
-			}
-			e.next.checkpoint = registry.Finality{Height: tip.Height, Block: tip.Hash(), Epoch: tip.Slot.Epoch,
-				L1Block: uint64(len(e.blocks))}
-		})
 	}
+}
+
+// postCheckpoint gives the light client the block at height h, and the tables of the roots up to it.
+func (e *simEthereum) postCheckpoint(h types.Height, blockAt func(types.Height) *types.Block) {
+	e.change(func() {
+		for epoch := types.Epoch(len(e.next.tables) - 2); e.params.Root(epoch) <= h; epoch++ {
+			root := blockAt(e.params.Root(epoch))
+			e.next.tables = append(e.next.tables, cmp.Or(root.Header.NextTable, e.next.tables[epoch+1]))
+		}
+		tip := blockAt(h)
+		e.next.checkpoint = registry.Finality{Height: h, Block: tip.Hash(), Epoch: tip.Slot.Epoch,
+			L1Block: uint64(len(e.blocks))}
+	})
 }

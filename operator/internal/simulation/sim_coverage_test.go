@@ -21,6 +21,9 @@ const (
 	simMemberSeconds   = "member-seconds"
 	simVoteSeconds     = "member-seconds with a vote due"
 	simLongEpochVotes  = "first votes after a fault in a long epoch"
+	simForcedEras      = "forced fallback eras"
+	simFaultEvents     = "fault events"
+	simBeaconOutputs   = "outputs of the beacon"
 	simStallChecks     = "checks during a disk stall"
 	simOutageChecks    = "checks without a quorum"
 	simReservedInFlood = "reserved transactions during floods"
@@ -47,7 +50,11 @@ func checkTotals(t *testing.T, totals map[string]int) {
 		percentOf(totals, simVoteSeconds, simMemberSeconds)) < simMinChecked {
 		t.Errorf("the checks must be active for at least %d%% of the time", simMinChecked)
 	}
-	for _, name := range []string{simLongEpochVotes, simStallChecks, simOutageChecks} {
+	names := []string{simLongEpochVotes, simStallChecks, simOutageChecks, simForcedEras}
+	for state := range simRestoreStates {
+		names = append(names, simCrashesDuring+state)
+	}
+	for _, name := range names {
 		if totals[name] == 0 {
 			t.Errorf("the fixed seeds had no %s", name)
 		}
@@ -64,14 +71,15 @@ func (s *sim) awaitOccasion(e simEvent) {
 			return false
 		}
 		switch e.Do {
-		case "leave", "rotate-key", "bad-batches", "junk":
+		case "leave", "rotate-key", "bad-batches", "junk", "damage":
 			return all((*simOperator).isMember)
 		case "bad-blobs":
 			return all((*simOperator).isMember) && s.supports(simBlobs)
 		case "flood":
 			return s.buyer == nil || s.buyer.ready && slices.ContainsFunc(s.buyer.sellers, (*simOperator).isUndisturbed)
 		case "lose-store", "lose-disk", "move", "lower-retention":
-			return all((*simOperator).hasDataToLose) && (!s.scenario.SlowHistory || s.historyHeight() > 0)
+			return all((*simOperator).hasDataToLose) && (!s.scenario.SlowHistory || s.historyHeight() > 0) &&
+				s.canReach(e.Crashes)
 		}
 		return true
 	})
@@ -102,6 +110,7 @@ func (s *sim) checkCoverage() error {
 	for _, r := range s.readers {
 		need(true, r.height > 0, r.name)
 	}
+	need(s.scenario.Beacon > 0, s.counts[simBeaconOutputs] > 0, "the slow beacon")
 	need(s.scenario.SlowHistory, s.slowBlocks.Load() > 0, "slow_history")
 	need(s.counts["relay"] > 0, s.hasRelayed(), "the relay")
 	need(s.anyRunning(func(o *simOperator) bool {

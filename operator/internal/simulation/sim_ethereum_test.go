@@ -25,8 +25,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The modeled Ethereum is about twenty times as fast as the real one, so that short faults have the effects of long
-// ones.
+// The Ethereum of a scenario is about twenty times as fast as the real one, so that short faults have the effects of
+// long ones.
 const (
 	simL1Address  = "ethereum.test:8545"
 	simL1Block    = 2 * time.Second
@@ -35,12 +35,24 @@ const (
 	simL1Window   = 100_800
 )
 
+// simL1Settings describes an Ethereum and the deployment on it. Distances are in L1 blocks.
+type simL1Settings struct {
+	blockTime    time.Duration
+	poll         time.Duration // How often nodes check for a new block, or 0 for their default.
+	finality     int           // The shortest distance from the head to the finalized block.
+	finalityStep int           // The number of blocks that become final together.
+	states       int           // The number of blocks whose state is served, or 0 for all.
+	window       uint64
+	params       types.Params
+	joiners      int // The first operators, which are not in the genesis table.
+}
+
 // simEthereum is a model of Ethereum behind real JSON-RPC, so that nodes read it with their own code. It only has the
 // contract functions that nodes need in order to start and to vote.
 type simEthereum struct {
 	w          *wan
 	deployment *deploy.Deployment
-	scenario   *simScenario
+	simL1Settings
 
 	mu        sync.Mutex // Guards the fields below.
 	blocks    []*simL1State
@@ -60,18 +72,18 @@ type simL1State struct {
 }
 
 // newSimEthereum starts the light client in block 2, and sets w.start.
-func newSimEthereum(w *wan, c *simScenario) *simEthereum {
-	e := &simEthereum{w: w, deployment: newSimDeployment(w), scenario: c, faults: map[string]int{},
+func newSimEthereum(w *wan, c simL1Settings) *simEthereum {
+	e := &simEthereum{w: w, deployment: newSimDeployment(w), simL1Settings: c, faults: map[string]int{},
 		byHash: map[common.Hash]*simL1State{}}
 	e.next.members = map[common.Address]committee.Member{}
 	e.mine()
 	e.mine()
-	e.startLightClient(w.members[c.Joiners:])
-	for range simL1Finality + 1 {
+	e.startLightClient(w.members[c.joiners:])
+	for e.finalized < 2 {
 		e.mine()
 	}
 	go func() {
-		for range time.Tick(simL1Block) {
+		for range time.Tick(c.blockTime) {
 			e.change(e.mine)
 		}
 	}()
@@ -101,7 +113,7 @@ func (e *simEthereum) mine() {
 	}
 	e.blocks, e.byHash[b.header.Hash()] = append(e.blocks, &b), &b
 	if e.faults["l1-no-finality"] == 0 {
-		e.finalized = max(0, number-simL1Finality)
+		e.finalized = max(0, number-e.finality) / e.finalityStep * e.finalityStep
 	}
 }
 
@@ -167,7 +179,7 @@ func (e *simEthereum) execute(r simRPCRequest) (any, error) {
 		return e.filterLogs(r.Params[0])
 	case "eth_call", "eth_getCode":
 		b := e.block(r.Params[1])
-		if b.header == nil || e.scenario.PrunedL1 && int(b.header.Number.Int64())+simL1States < len(e.blocks) {
+		if b.header == nil || e.states > 0 && int(b.header.Number.Int64())+e.states < len(e.blocks) {
 			return nil, errors.New("historical state is not available")
 		}
 		if r.Method == "eth_getCode" {

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"strings"
 	"sync"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
 
@@ -22,6 +24,9 @@ var simActions = map[string]func(*sim, simEvent){
 	"restart":          onEachNode((*simOperator).restart),
 	"lose-store":       oneAfterAnother((*simOperator).loseStore),
 	"lose-disk":        oneAfterAnother((*simOperator).loseDisk),
+	"damage":           oneAfterAnother((*simOperator).damage),
+	"overload":         onEachNode((*simOperator).overload),
+	"fallback":         (*sim).forceFallback,
 	"move":             oneAfterAnother((*simOperator).move),
 	"lower-retention":  onEachNode((*simOperator).lowerRetention),
 	"partition":        onEachNode((*simOperator).separate),
@@ -48,6 +53,11 @@ var simActions = map[string]func(*sim, simEvent){
 	"full-node":        (*sim).startFullNode,
 	"archive":          (*sim).startFullNode,
 }
+
+// simFaults lists the events that are not part of normal operation.
+var simFaults = strings.Fields(`abandon bad-batches bad-blobs censor crash crash-hubs damage dead-connections fallback
+	flood full-disk junk l1-no-finality l1-stall l1-unreachable lose-disk lose-store no-checkpoints offline overload
+	partition restart slow-indexer stalled-disk`)
 
 // onEachNode applies an action to all nodes of an event at the same time.
 func onEachNode(action func(*simOperator, simEvent)) func(*sim, simEvent) {
@@ -78,12 +88,26 @@ func (s *sim) isEthereumImpaired() bool {
 	return s.active["l1-stall"]+s.active["l1-unreachable"]+s.active["l1-no-finality"] > 0
 }
 
-func (s *sim) upgrade(simEvent) {
+// simRelease holds the admin's latest choices.
+type simRelease struct {
+	protocol types.Protocol
+	hubsFrom uint16 // The committee size at which hubs start, or 0 if the admin has not chosen one.
+}
+
+func (s *sim) announceRelease() {
+	version := registry.VersionWith("v1.0.0", s.release.protocol)
+	if s.release.hubsFrom != 0 {
+		version = registry.VersionWithHubs("v1.0.0", max(s.release.protocol, types.ProtocolHubs), s.release.hubsFrom)
+	}
 	s.ethereum.change(func() {
 		s.ethereum.emit(s.ethereum.deployment.EspressoAVS, bindings.EspressoAVSMetaData, "ReleaseNotice",
-			[]common.Hash{{1}}, registry.VersionWith("v1.0.0", operatortest.NewestProtocol),
-			uint64(time.Now().Unix()), "")
+			[]common.Hash{{1}}, version, uint64(time.Now().Unix()), "")
 	})
+}
+
+func (s *sim) upgrade(simEvent) {
+	s.release.protocol = operatortest.NewestProtocol
+	s.announceRelease()
 	s.sleepUntil(func() bool { return s.currentTable().Protocol() == operatortest.NewestProtocol })
 }
 

@@ -73,7 +73,9 @@ func (e *simExcuses) noteServed(newest time.Time) time.Time {
 func (o *simOperator) isOn() bool { return o.holds == 0 && !o.diskFull.Load() }
 
 // works reports whether the operator's machine, disk and line work. The node itself must do everything else.
-func (o *simOperator) works() bool { return o.isOn() && !o.stalled && o.lineFaults == 0 }
+func (o *simOperator) works() bool {
+	return o.isOn() && !o.stalled && !o.overloaded && o.lineFaults == 0
+}
 
 func (o *simOperator) hasRegisteredKey() bool { return o.member.Key.Equal(o.key.Public()) }
 

@@ -58,6 +58,19 @@ func (g *simGenerator) hasEpochs() bool { return g.epochBlocks < simLongEpoch }
 
 func newSimScenario(seed uint64) *simScenario {
 	g := &simGenerator{Rand: rand.New(rand.NewPCG(seed, 1)), simScenario: simScenario{Seed: seed}}
+	if g.isShort() {
+		g.chooseShort()
+	} else {
+		g.chooseLong()
+	}
+	g.addConditions()
+	slices.SortStableFunc(g.Events, func(a, b simEvent) int { return a.At - b.At })
+	return &g.simScenario
+}
+
+// chooseLong combines any features and faults, including floods and outages of several minutes.
+func (g *simGenerator) chooseLong() {
+	seed := g.Seed
 	if g.hasHubs() {
 		g.chooseHubs()
 	} else {
@@ -80,8 +93,6 @@ func newSimScenario(seed uint64) *simScenario {
 	g.addJunk(rand.New(rand.NewPCG(seed, 57)))
 	g.addDiskLosses(rand.New(rand.NewPCG(seed, 11)))
 	g.addCensorship(rand.New(rand.NewPCG(seed, 60)))
-	slices.SortStableFunc(g.Events, func(a, b simEvent) int { return a.At - b.At })
-	return &g.simScenario
 }
 
 // chooseNetwork mostly chooses the newest protocol. Running networks still have the older ones, and upgrade from them.
@@ -293,6 +304,7 @@ func (g *simGenerator) addDiskLosses(r *rand.Rand) {
 	if r.IntN(100) >= percent || len(light) == 0 || !g.hasEpochs() || g.Window > 0 || g.has("leave", "rotate-key") {
 		return
 	}
+	g.SlowHistory = false // The event waits until the node has its whole history again.
 	r.Shuffle(len(light), func(i, j int) { light[i], light[j] = light[j], light[i] })
 	g.add(simEvent{At: g.faultsEnd, Do: "lose-disk", For: 1 + r.IntN(10), Alone: true,
 		Nodes: slices.Sorted(slices.Values(light[:1+r.IntN(min(3, len(light)))]))})

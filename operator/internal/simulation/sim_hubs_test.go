@@ -4,69 +4,26 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
-	"github.com/ethereum/go-ethereum/common"
-
-	"github.com/espresso-avs/espresso/avs/registry"
-	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
 
 // This file has the scenarios, the events and the checks for hubs.
 
 const (
 	// simFirstNewSeed is the lowest seed at which a hunt starts. A quarter of the seeds from here have hubs. The lower
-	// ones have none, so that the fixed seeds keep their scenarios.
+	// ones have none, and are all long.
 	simFirstNewSeed = 1_000_000_000_000
 	// simFirstHubSeed is the seed from which all scenarios have hubs.
 	simFirstHubSeed = 1_000_000_000_000_000
 )
 
 const simReservedAtLeaves = "reserved transactions at leaves" // An entry of sim.counts.
-
-// A running network selects hubs. Its last two operators have no socket, so they become leaves.
-func TestWholeNodeSimulationPassesCrashesOfAHubAndALeaf(t *testing.T) {
-	runSimIfRequested(t)
-	testsize.Slow(t)
-	t.Parallel()
-	scenario := &simScenario{Seed: 1, Network: fmt.Sprintf("n=5,closed=2,epoch=24,protocol=%d", types.ProtocolHubs),
-		Checkpoint: 20, Traffic: []string{simOrdinary}, Operators: slices.Repeat([]simSettings{{Config: "{}"}}, 5),
-		Events: []simEvent{
-			{Do: "hubs-on"},
-			{At: 5, Do: "client"},
-			{At: 10, Do: "crash", For: 5, Nodes: []int{4}},
-			{At: 10, Do: "crash", For: 5, Nodes: []int{0}, Alone: true},
-		}}
-	if f := runSim(t, scenario).Failure; f != nil {
-		t.Errorf("FAULT %s", f.Text)
-	}
-}
-
-// All hubs crash in the first seed, and the roles change in the next two. Each of the others has found a fault.
-func TestWholeNodeSimulationPassesSeedsWithHubs(t *testing.T) {
-	runSimIfRequested(t)
-	testsize.FullOnly(t)
-	t.Parallel()
-	runSimSeeds(t, simFirstHubSeed+4, simFirstHubSeed+5, simFirstHubSeed+6,
-		simFirstHubSeed+14,   // Most hubs of a new epoch are on the other side of a partition.
-		simFirstHubSeed+1010, // A new operator becomes a hub before it has fetched the previous epoch.
-		simFirstHubSeed+2001, // One of four hubs is offline for many epochs.
-		simFirstHubSeed+3009, // A node accepts a fair transaction, and then syncs through old epochs with hubs.
-		simFirstHubSeed+3021, // All holders of a certified batch restart just after a change of hubs.
-		simFirstHubSeed+3502, // The indexers of two hubs are several epochs behind.
-		simFirstHubSeed+3509, // A flood keeps the transactions of expired batches at a former hub.
-		simFirstHubSeed+7003, // Ethereum is unreachable at an epoch root.
-		simFirstHubSeed+7013, // A leaf competes with the clients of its hubs during a flood.
-		simFirstHubSeed+7037, // After hubs, the operators of a quorum need circuits during a flood.
-		simFirstHubSeed+7041, // An operator is offline in the fallback eras of several epoch roots.
-	)
-}
 
 func (g *simGenerator) hasHubs() bool {
 	return g.Seed >= simFirstHubSeed || g.Seed >= simFirstNewSeed && g.Seed%8 < 2
@@ -83,7 +40,7 @@ func (g *simGenerator) chooseHubs() {
 	if g.losesHubs() {
 		g.chooseNetworkThatLosesHubs()
 	}
-	g.final, g.faultsAt = types.ProtocolHubs, 20+r.IntN(60)
+	g.final, g.faultsAt = operatortest.NewestProtocol, 20+r.IntN(60)
 	g.Checkpoint, g.PrunedL1 = pickOne(r, 5, 20, 60), g.chance(70)
 	g.Network = fmt.Sprintf("n=%d,closed=%d,epoch=%d,protocol=%d,skew=%v,mbit=%v,far=%d", g.operators, g.closed,
 		g.epochBlocks, g.final, g.stakeSkew, g.mbit, r.IntN(2))
@@ -114,11 +71,8 @@ func (g *simGenerator) badAuthors() []int {
 
 // announceHubs posts the admin's release notice with the committee size at which hubs start.
 func (s *sim) announceHubs(from uint16) {
-	s.ethereum.change(func() {
-		s.ethereum.emit(s.ethereum.deployment.EspressoAVS, bindings.EspressoAVSMetaData, "ReleaseNotice",
-			[]common.Hash{{1}}, registry.VersionWithHubs("v1.0.0", types.ProtocolHubs, from),
-			uint64(time.Now().Unix()), "")
-	})
+	s.release.hubsFrom = from
+	s.announceRelease()
 }
 
 func (s *sim) hasHubs() bool { return s.blocks[s.height()].WithHubs() }

@@ -132,6 +132,10 @@ func (s *sim) addBlock(b *simBlock) {
 	if _, ok := b.Overdue(); ok {
 		s.counts["overdue batches"]++
 	}
+	if !b.Header.BeaconOutput.IsZero() {
+		s.counts[simBeaconOutputs]++
+	}
+	s.checkRenewal(b)
 	b.at = time.Now()
 	s.notef("chain", "%v", b)
 	s.blocks, s.orderedSize = append(s.blocks, b), s.orderedSize+len(b.payload)

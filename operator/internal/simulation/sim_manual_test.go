@@ -124,33 +124,29 @@ func oneAfterAnother(action func(*simOperator, simEvent)) func(*sim, simEvent) {
 
 // loseStore follows "Remove the store" in docs/operators/storage.md.
 func (o *simOperator) loseStore(e simEvent) {
-	o.switchOff(false)
-	o.s.sleepSeconds(e.For)
-	o.loseData(e.Do, "store")
-	o.switchOn()
+	o.loseAndCrash(e, func() { o.loseData(e.Do, "store") })
 }
 
 // loseDisk follows "If your disk dies" in docs/operators/keys.md. The operator only restores its keystore, and creates
 // no new vault. A remote signer keeps its own. The event lasts until the node has its shares again and votes.
 func (o *simOperator) loseDisk(e simEvent) {
 	s := o.s
-	o.switchOff(false)
-	s.sleepSeconds(e.For)
-	files, err := os.ReadDir(o.cfg.DataDir)
-	s.must(err)
-	var names []string
-	for _, file := range files {
-		if !s.scenario.Operators[o.index].Signer || file.Name() != filepath.Base(o.cfg.Key.Vault) {
-			names = append(names, file.Name())
+	o.loseAndCrash(e, func() {
+		files, err := os.ReadDir(o.cfg.DataDir)
+		s.must(err)
+		var names []string
+		for _, file := range files {
+			if !s.scenario.Operators[o.index].Signer || file.Name() != filepath.Base(o.cfg.Key.Vault) {
+				names = append(names, file.Name())
+			}
 		}
-	}
-	o.loseData(e.Do, names...)
-	o.recordLost = !s.scenario.Operators[o.index].Signer
-	o.switchOn()
-	s.sleepUntil(func() bool { return o.synced && !o.recordLost })
-	s.sleepUntil(func() bool {
-		return o.serving() != nil && len(o.brokenPromises(func(p *simPromise) bool { return p.lostBy != "" })) == 0
+		o.loseData(e.Do, names...)
+		o.recordLost = !s.scenario.Operators[o.index].Signer
 	})
+	s.sleepUntil(func() bool { return o.synced && !o.recordLost })
+	for o.serving() == nil || len(o.brokenPromises(func(p *simPromise) bool { return p.lostBy != "" })) > 0 {
+		s.sleep(simPromiseDelay)
+	}
 }
 
 // checkRecovery runs every second. A node without its safety record may wait for the second epoch after the one in

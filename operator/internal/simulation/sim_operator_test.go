@@ -4,9 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
-	"os"
-	"path/filepath"
 	"runtime/pprof"
 	"slices"
 	"strings"
@@ -14,13 +11,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rs/zerolog"
-
-	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/internal/testutil/simdisk"
@@ -48,6 +41,7 @@ type simOperator struct {
 	synced     bool // False from the loss of the store until the node has reached the tip.
 	recordLost bool // Set from the loss of its safety record until it must vote again.
 	stalled    bool // Set while its disk does not respond.
+	overloaded bool
 	diskFull   atomic.Bool
 	slow       atomic.Bool  // If set, the indexer makes no progress.
 	fault      atomic.Int32 // The authorFault for its batches.
@@ -82,6 +76,7 @@ type simProcess struct {
 	stop     context.CancelFunc
 	stopping atomic.Bool // Set once the simulation has caused the node to end.
 	killed   atomic.Bool
+	syncing  atomic.Bool  // Set while it fetches the state at a checkpoint.
 	voted    atomic.Int64 // The time of the last vote, in Unix seconds.
 	expected time.Time    // The time since which the node has been running as a member.
 	advanced time.Time    // When the API's tip last rose.
@@ -113,6 +108,9 @@ func (s *sim) newOperator(i int) *simOperator {
 	s.must(decodeKnownYAML(s.scenario.Operators[i].Config, &o.cfg))
 	o.voting.fault = s.began.Add(simDeliveryLimit - simRecoveryLimit) // A new network must start sooner.
 	o.signed.votes, o.signed.whole = map[types.Vote]bool{}, map[types.Hash]bool{}
+	if o.setHardware(""); s.scenario.Operators[i].Signer { // The client of a remote signer waits with a sync.Mutex.
+		s.machines[i].meterDisk(o.cfg.DataDir, "store", "vault")
+	}
 	var err error
 	o.disk, err = simdisk.Attach(o.cfg.DataDir)
 	s.must(err)
@@ -165,28 +163,23 @@ func (o *simOperator) supervise() {
 
 // runProcess starts the node as `espresso operator run` does. It runs without the turn.
 func (o *simOperator) runProcess(ctx context.Context, p *simProcess) error {
-	s, log := o.s, zerolog.Nop()
-	if level, err := zerolog.ParseLevel(os.Getenv(simLogVariable)); err == nil && level != zerolog.NoLevel {
-		log = zerolog.New(os.Stdout).Level(level).With().Timestamp().Int("node", o.index).Logger()
-	}
+	s, log := o.s, nodeLog(o.index)
 	signer, closeSigner := o.openSigner(p)
 	defer closeSigner()
 	l1 := s.dialEthereum(log, simL1Line{httpx.NewClient(httpx.ClientOptions{}), o})
 	defer l1.Close()
-	s.must(l1.Resume(filepath.Join(o.cfg.DataDir, "l1.position")))
-	genesis, err := daemon.AwaitStart(ctx, l1, s.ethereum.deployment, log,
-		filepath.Join(o.cfg.DataDir, "genesis.json"))
-	if err != nil {
-		return err
+	deps := operator.Dependencies{Keeper: signer, Log: log, Escrow: operatortest.BuilderAccount{},
+		Vouchers: operatortest.RichPayers{}}
+	*inspect.HooksOf(&deps) = inspect.Hooks{
+		Crypto:         &s.audit,
+		Peers:          o.batchPeers,
+		PromisedPeriod: o.period,
+		SquaringDelay:  time.Duration(s.scenario.Beacon) * time.Second / slowBeaconSteps,
+		Syncing:        p.syncing.Store,
+		BeforeIndex:    o.indexBrake(p),
+		BeforeClose:    func() { s.withTurn(func() { p.ended = true }) },
 	}
-	start, err := operator.FromRegistry(genesis)
-	s.must(err)
-	ethereum := operator.NewEthereum(l1, s.ethereum.deployment)
-	deps := operator.Dependencies{Start: start, L1: ethereum, Keeper: signer, Now: time.Now, Log: log,
-		Escrow: operatortest.BuilderAccount{}, Vouchers: operatortest.RichPayers{}, TreeFrom: s.setup.treeFrom}
-	*inspect.HooksOf(&deps) = inspect.Hooks{Network: s.hosts[o.index], Crypto: &s.audit, BeforeIndex: o.indexBrake(p),
-		PromisedPeriod: o.period, Peers: o.batchPeers, BeforeClose: func() { s.withTurn(func() { p.ended = true }) }}
-	node, err := daemon.AwaitNode(ctx, o.cfg, deps, ethereum)
+	node, err := s.openNode(ctx, o.index, o.cfg, l1, deps)
 	if err != nil {
 		return err
 	}
@@ -211,13 +204,6 @@ func (o *simOperator) batchPeers(honest batches.Peers) batches.Peers {
 		}
 		return fault
 	}}
-}
-
-func (s *sim) dialEthereum(log zerolog.Logger, line http.RoundTripper) *chain.Chain {
-	l1, err := chain.New(chain.Config{URLs: []string{"http://" + simL1Address}, ChainID: s.start.Domain.ChainID,
-		Log: log, Interval: simL1Block, Transport: line})
-	s.must(err)
-	return l1
 }
 
 // historyHeight returns the height before which a new node needs no payload for its work at the tip.
@@ -260,6 +246,7 @@ func (o *simOperator) switchOff(kill bool) {
 	var image simdisk.Image
 	if kill {
 		synctest.Wait()
+		o.countCrash()
 		image = o.disk.Image(".")
 		s.hosts[o.index].SetDown(true)
 	}

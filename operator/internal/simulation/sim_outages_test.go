@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 )
 
-// This file has the events in which a line or a disk stops responding without an error.
+// This file has the events in which a line, a disk or a processor stops responding without an error.
 
 var simDirections = map[string]simnet.Direction{
 	"": simnet.BothWays, "incoming": simnet.Incoming, "outgoing": simnet.Outgoing,
@@ -177,4 +177,25 @@ func (s *sim) runAlone(action func()) {
 	action()
 	s.sleepUntil(allVote)
 	s.alone = false
+}
+
+// overload makes the machine far too slow. It ends early if the node is stopped.
+func (o *simOperator) overload(e simEvent) {
+	s := o.s
+	s.sleepUntil(func() bool { return o.serving() != nil && !o.overloaded })
+	p, ended := o.process, after(time.Duration(e.For)*time.Second)
+	o.overloaded = true
+	o.setHardware(e.Hardware)
+	s.updateExcuses()
+	s.sleepUntil(func() bool { return o.serving() != p || ended() })
+	o.setHardware("")
+	o.overloaded = false
+}
+
+// setHardware gives the machine its speed from the scenario, with the given changes.
+func (o *simOperator) setHardware(changes string) {
+	settings, err := o.s.setup.with(o.s.scenario.Operators[o.index].Hardware + "," + changes)
+	o.s.must(err)
+	o.s.must(errorIf(o.s.setup.isFree() && !settings.isFree(), "hardware needs a network that sets cpu or sync"))
+	o.s.machines[o.index].setHardware(settings.hardware)
 }

@@ -34,7 +34,7 @@ func (o *simOperator) openSigner(p *simProcess) (_ operator.Signer, closeAll fun
 	v, err := open(o.cfg.Key.Vault, o.key, s.start.Domain)
 	s.must(err)
 	if !s.scenario.Operators[o.index].Signer {
-		return simSigner{v, o, p}, func() { s.must(v.Close()) }
+		return simSigner{meteredSigner{v, s.machines[o.index]}, o, p}, func() { s.must(v.Close()) }
 	}
 	var pairs [2]tls.Certificate
 	for i := range pairs {
@@ -54,7 +54,7 @@ func (o *simOperator) openSigner(p *simProcess) (_ operator.Signer, closeAll fun
 	c, err := remote.Dial(ctx, remote.ClientConfig{Address: address, Certificate: pairs[1],
 		Server: pairs[0].Certificate[0], Domain: s.start.Domain})
 	s.must(err)
-	return simSigner{c, o, p}, func() {
+	return simSigner{meteredSigner{c, s.machines[o.index]}, o, p}, func() {
 		_ = c.Close()
 		stop()
 		serving.Wait()
@@ -85,10 +85,10 @@ func (k simSigner) Persist(record []byte, about ...types.Statement) error {
 }
 
 func (k simSigner) Sign(statement types.Statement) (types.Signature, error) {
+	signature, err := k.simKeeper.Sign(statement)
 	if k.p.killed.Load() {
 		return types.Signature{}, errors.New("the process was killed")
 	}
-	signature, err := k.simKeeper.Sign(statement)
 	if err != nil {
 		return signature, err
 	}

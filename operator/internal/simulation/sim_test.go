@@ -10,12 +10,15 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	"gopkg.in/yaml.v3"
 
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
@@ -24,10 +27,16 @@ import (
 
 // The files sim_*_test.go are the randomized simulation of whole nodes, which docs/internals/simulation.md describes.
 
-// simFixedSeeds use every event together. The first simQuickSeeds of them run for every change.
-var simFixedSeeds = []uint64{346, 26, 502, 3357, 2959, 1462, 205, 3977, 313, 331, 149, 285, 863}
+// simQuickSeeds are short, and run for every change. Together, they have every kind of traffic, hubs, an upgrade, and a
+// crash in each of simRestoreStates.
+var simQuickSeeds = []uint64{1000000700001, 1000000700029, 1000000700050, 1000000700051, 1000000700052, 1000000700060,
+	1000000700015}
 
-const simQuickSeeds = 5
+// simFixedSeeds add long ones, and use every event together.
+var simFixedSeeds = slices.Concat(
+	[]uint64{346, 26, 502, 3357, 2959, 1462, 205, 3977, 313, 331, 149, 285, 863},
+	[]uint64{simFirstHubSeed + 8, simFirstHubSeed + 36, simFirstHubSeed + 64, simFirstHubSeed + 155},
+	simQuickSeeds)
 
 const (
 	simSeedsVariable    = "NODE_SEEDS"
@@ -47,52 +56,56 @@ func TestWholeNodeSimulation(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.Slow(t)
 	t.Parallel()
-	totals := map[string]int{}
 	seeds, fixed := simSeeds(t)
-	for seed := range seeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			r := runSim(t, loadSimScenario(t, seed))
-			for name, count := range r.Counts {
-				totals[name] += count
+	totals := runSims(t, func(yield func(string, *simScenario) bool) {
+		for seed := range seeds {
+			if !yield(fmt.Sprint(seed), loadSimScenario(t, seed)) {
+				return
 			}
-			if r.Failure != nil {
-				t.Errorf("FAULT %s", r.Failure.Text)
-			}
-			totals["seeds"]++
-		})
-	}
-	if t.Log("totals:", totals); totals["seeds"] == 0 {
-		t.Fatal("no seed ran")
-	}
+		}
+	})
 	if t.Log(describeChecks(totals)); fixed {
 		checkTotals(t, totals)
 	}
 }
 
-// Each of these seeds has found a fault.
+// Each of these scenarios has found a fault, which its first lines describe.
 func TestWholeNodeSimulationPassesEarlierFailures(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.FullOnly(t)
 	t.Parallel()
-	runSimSeeds(t,
-		8, 22, 261859992440, 578949111863, // Free traffic saturates slow uplinks, also next to a reservation.
-		454339436066, 726258764969, // Nodes join during an overload.
-		726258764961, // Tiny fair submissions become padded lists.
-		454339436072, // A node restarts with batches during its first sync.
-		266583823573, // Ethereum fails before the members have read a new operator's registration.
-		266583823556, // An operator that is a quorum alone is the only source for three other nodes.
-		904780753769, // Clients download the history through slow uplinks.
-	)
+	runSims(t, maps.All(readSimScenarios(t, "failures")))
 }
 
-func runSimSeeds(t *testing.T, seeds ...uint64) {
-	for _, seed := range seeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			if f := runSim(t, newSimScenario(seed)).Failure; f != nil {
-				t.Errorf("FAULT %s", f.Text)
-			}
+// runSims runs one scenario per core at a time, each as a subtest. It returns the sum of their counts.
+func runSims(t *testing.T, scenarios iter.Seq2[string, *simScenario]) map[string]int {
+	var running errgroup.Group
+	var mu sync.Mutex // Guards totals.
+	totals, began := map[string]int{}, time.Now()
+	running.SetLimit(runtime.GOMAXPROCS(0))
+	for name, scenario := range scenarios {
+		running.Go(func() error {
+			t.Run(name, func(t *testing.T) {
+				r := runSim(t, scenario)
+				if r.Failure != nil {
+					t.Errorf("FAULT %s", r.Failure.Text)
+				}
+				mu.Lock()
+				defer mu.Unlock()
+				for name, count := range r.Counts {
+					totals[name] += count
+				}
+				totals["seeds"]++
+			})
+			return nil
 		})
 	}
+	_ = running.Wait() // The subtests report their own failures.
+	if t.Log("totals:", totals); totals["seeds"] == 0 {
+		t.Fatal("no seed ran")
+	}
+	t.Logf("%.0f fault events per hour", float64(totals[simFaultEvents])/time.Since(began).Hours())
+	return totals
 }
 
 // runSim runs a scenario in a new process, in which the test must call runSimIfRequested. If the test fails, it prints
@@ -136,7 +149,7 @@ func simSeeds(t *testing.T) (_ iter.Seq[uint64], fixed bool) {
 	case os.Getenv("HUNT_FOR") != "":
 		seeds = []uint64{simFirstNewSeed + rand.Uint64N(1e12)}
 	default:
-		seeds, fixed = simFixedSeeds[:testsize.Choose(len(simFixedSeeds), simQuickSeeds)], true
+		seeds, fixed = testsize.Choose(simFixedSeeds, simQuickSeeds), true
 	}
 	return func(yield func(uint64) bool) {
 		for i := 0; testsize.More(t, i < len(seeds)); i++ {
@@ -152,10 +165,27 @@ func loadSimScenario(t *testing.T, seed uint64) *simScenario {
 	if path == "" {
 		return newSimScenario(seed)
 	}
+	return readSimScenario(t, path)
+}
+
+// readSimScenarios returns the scenarios in a directory of testdata, by name.
+func readSimScenarios(t *testing.T, dir string) map[string]*simScenario {
+	files, err := os.ReadDir(filepath.Join("testdata", dir))
+	if err != nil {
+		t.Fatal(err)
+	}
+	scenarios := map[string]*simScenario{}
+	for _, f := range files {
+		scenarios[strings.TrimSuffix(f.Name(), ".yaml")] = readSimScenario(t, filepath.Join("testdata", dir, f.Name()))
+	}
+	return scenarios
+}
+
+func readSimScenario(t *testing.T, path string) *simScenario {
 	var scenario simScenario
 	raw, err := os.ReadFile(path)
 	if err = errors.Join(err, decodeKnownYAML(string(raw), &scenario)); err != nil {
-		t.Fatalf("%s: %v", simScenarioVariable, err)
+		t.Fatalf("%s: %v", path, err)
 	}
 	return &scenario
 }
@@ -186,8 +216,8 @@ func runSimProcess(t *testing.T) {
 // A printed scenario must describe the same run when it is read again, and the fixed seeds must use every event.
 func TestSimScenariosRoundTripAndCoverAllEvents(t *testing.T) {
 	unused := maps.Clone(simActions)
-	withHubs := []uint64{simFirstHubSeed, simFirstHubSeed + 1, simFirstHubSeed + 2, simFirstHubSeed + 4}
-	for _, seed := range slices.Concat(simFixedSeeds, withHubs) {
+	readSimScenarios(t, "failures")
+	for _, seed := range simFixedSeeds {
 		want, got := newSimScenario(seed), &simScenario{}
 		if err := decodeKnownYAML(want.String(), got); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("seed %d: got %+v (%v), want %+v", seed, *got, err, *want)

@@ -8,36 +8,40 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// This file prints the timeline of a run if NODE_LOG is set. A replay is not exact, so a rare failure must be explained
-// from the run in which it occurred.
+// This file records the timeline of a run. A replay is not exact, so a rare failure must be explained from the run in
+// which it occurred. If NODE_LOG is set, the timeline is printed at once, and also has the state of each node.
 
 // simSlowTransaction is the age from which the timeline lists the nodes that hold a transaction.
 const simSlowTransaction = 5 * time.Second
 
-// simTimeline holds the last state that was printed for each subject. It is nil if nothing is printed.
-type simTimeline map[string]string
-
-func newSimTimeline() simTimeline {
-	if os.Getenv(simLogVariable) == "" {
-		return nil
-	}
-	return simTimeline{}
+// simTimeline holds the last state of each subject.
+type simTimeline struct {
+	verbose bool
+	states  map[string]string
+	lines   []string // The changes that have not been printed.
 }
 
-// notef prints the state of a subject if it has changed.
+func newSimTimeline() simTimeline {
+	return simTimeline{verbose: os.Getenv(simLogVariable) != "", states: map[string]string{}}
+}
+
+// notef records the state of a subject if it has changed.
 func (s *sim) notef(subject, format string, args ...any) {
-	if s.timeline == nil {
+	t, state := &s.timeline, fmt.Sprintf(format, args...)
+	if state == t.states[subject] {
 		return
 	}
-	if state := fmt.Sprintf(format, args...); state != s.timeline[subject] {
-		s.timeline[subject] = state
-		_, _ = fmt.Fprintf(s.t.Output(), "%6.1f s, %s: %s\n", time.Since(s.began).Seconds(), subject, state)
+	t.states[subject] = state
+	if line := fmt.Sprintf("%6.1f s, %s: %s\n", time.Since(s.began).Seconds(), subject, state); t.verbose {
+		_, _ = fmt.Fprint(s.t.Output(), line)
+	} else {
+		t.lines = append(t.lines, line)
 	}
 }
 
 // noteStates runs every second.
 func (s *sim) noteStates() {
-	if s.timeline == nil {
+	if !s.timeline.verbose {
 		return
 	}
 	for _, o := range s.operators {

@@ -1,56 +1,43 @@
 package simulation
 
 import (
-	"cmp"
-	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"net"
-	"net/http"
-	"os"
-	"path/filepath"
 	"runtime/pprof"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/httpx"
-	"github.com/espresso-avs/espresso/internal/testutil/simnet"
-	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
-	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
 
 // sim is a running scenario. Its own goroutines take turns: only the holder of turn may use its fields, and it passes
 // the turn on while it waits. A mutex would not do, because virtual time stops while a goroutine waits for one.
 type sim struct {
-	*wan
+	*simNetwork
 	simLedger
-	turn          chan struct{}
-	scenario      *simScenario
-	random        *rand.Rand
-	began         time.Time
-	ethereum      *simEthereum
-	audit         simAudit
-	timeline      simTimeline
-	blobLog       simBlobLog
-	buyer         *simBuyer // Nil without reserved traffic.
-	operators     []*simOperator
-	readers       []*simReader
-	users         *simnet.Host   // Runs the clients, the full nodes, the relay and the builder.
-	local         sync.Map       // The *pipetest.Listener of each server that is reached without delay, by address.
-	active        map[string]int // The number of events of each kind that are in progress.
-	counts        map[string]int
-	restoring     bool                  // If set, an operator has lost its data and is syncing.
-	alone         bool                  // Set while runAlone runs an event.
-	quiet         bool                  // If set, users submit no more transactions.
-	historyDue    atomic.Bool           // If set, history is no longer slow.
-	healthChecked map[*simOperator]bool // The nodes whose health was checked in this second.
+	turn           chan struct{}
+	scenario       *simScenario
+	random         *rand.Rand
+	began          time.Time
+	audit          simAudit
+	timeline       simTimeline
+	blobLog        simBlobLog
+	buyer          *simBuyer // Nil without reserved traffic.
+	operators      []*simOperator
+	readers        []*simReader
+	active         map[string]int // The number of events of each kind that are in progress.
+	counts         map[string]int
+	restoring      bool // If set, an operator has lost its data and is syncing.
+	alone          bool // Set while runAlone runs an event.
+	leadersBlocked bool // Set while forceFallback runs an event.
+	release        simRelease
+	quiet          bool                  // If set, users submit no more transactions.
+	historyDue     atomic.Bool           // If set, history is no longer slow.
+	healthChecked  map[*simOperator]bool // The nodes whose health was checked in this second.
 
 	draws            map[types.Epoch]uint64 // See noteTerms.
 	term             types.Epoch
@@ -62,71 +49,22 @@ type sim struct {
 	slowBlocks       atomic.Int64               // The number of old blocks that were slow to index.
 }
 
-// simHostKey is the key of the context value that holds the host from which a service connects.
-type simHostKey struct{}
-
 func newSim(t *testing.T, scenario *simScenario) *sim {
-	s := &sim{wan: newWANHosts(t, scenario.Network), scenario: scenario, turn: make(chan struct{}, 1),
+	w := newWANHosts(t, scenario.Network)
+	s := &sim{simNetwork: newSimNetwork(w, scenario.ethereum(w)), scenario: scenario, turn: make(chan struct{}, 1),
 		random: rand.New(rand.NewPCG(scenario.Seed, 2)), began: time.Now(), active: map[string]int{},
 		counts: map[string]int{}, healthChecked: map[*simOperator]bool{}, loads: map[int]time.Time{},
 		draws: map[types.Epoch]uint64{}, timeline: newSimTimeline()}
+	s.release.protocol = types.Protocol(w.setup.protocol)
 	s.turn <- struct{}{}
 	if len(scenario.Operators) != len(s.hosts) {
 		t.Fatalf("the scenario lists %d operators, but n is %d", len(scenario.Operators), len(s.hosts))
 	}
-	s.users = s.links.AddHost(1000)
-	s.users.SetZone(simnet.AnyZone)
-	httpx.DialContext, httpx.ListenTCP = s.dialSocket, s.listenSocket
-	httpx.SharedTransport = httpx.NewClient(httpx.ClientOptions{}).Transport
-	for i, host := range s.hosts { // A socket does not have to name the network key, which changes with the machine.
-		if !s.setup.amongLast(i, s.setup.closed) {
-			s.start.Sockets[i] = host.Addr().String() + ":9470"
-		}
-	}
-	s.ethereum = newSimEthereum(s.wan, scenario)
-	go func() { _ = http.Serve(s.listenLocally(simL1Address), s.ethereum) }()
-	raw, err := s.ethereum.deployment.Encode()
-	s.must(errors.Join(err, os.WriteFile(s.path("deployment.json"), raw, 0o600)))
 	s.simLedger.begin(&s.start)
 	for i := range s.hosts {
 		s.operators = append(s.operators, s.newOperator(i))
 	}
 	return s
-}
-
-func (s *sim) path(name string) string {
-	return filepath.Join(os.Getenv(operatortest.DirVariable), name)
-}
-
-func (s *sim) listenLocally(address string) net.Listener {
-	l := pipetest.New()
-	s.local.Store(address, l)
-	return l
-}
-
-func (s *sim) dialSocket(ctx context.Context, network, address string) (net.Conn, error) {
-	if l, ok := s.local.Load(address); ok {
-		conn, err := l.(*pipetest.Listener).Client().Transport.(*http.Transport).DialContext(ctx, network, address)
-		if err == nil && address != simL1Address {
-			conn = signerPipe{conn}
-		}
-		return conn, err
-	}
-	host, _ := ctx.Value(simHostKey{}).(*simnet.Host)
-	conn, err := cmp.Or(host, s.users).Dial(ctx, address)
-	if err == nil {
-		simnet.KeepAlive(conn, simKeepAlive)
-	}
-	return conn, err
-}
-
-func (s *sim) listenSocket(address string) (net.Listener, error) {
-	for _, host := range s.hosts {
-		if strings.HasPrefix(address, host.Addr().String()+":") {
-			return host.Listen(address)
-		}
-	}
-	return s.users.Listen(address)
 }
 
 // withTurn calls f from a goroutine that does not have the turn.
@@ -169,6 +107,9 @@ func (s *sim) failf(format string, args ...any) {
 
 func (s *sim) runEvent(e simEvent) {
 	s.counts[e.Do]++
+	if slices.Contains(simFaults, e.Do) {
+		s.counts[simFaultEvents]++
+	}
 	s.active[e.Do]++
 	s.notef("event", "%s of %v begins", e.Do, e.Nodes)
 	simActions[e.Do](s, e)
@@ -211,6 +152,7 @@ func (s *sim) runScenario() {
 		}
 	}
 	if s.failure.Load() != nil {
+		s.t.Logf("the timeline:\n%s", strings.Join(s.timeline.lines, ""))
 		for _, o := range s.operators {
 			s.t.Log(o)
 		}

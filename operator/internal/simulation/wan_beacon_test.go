@@ -29,12 +29,12 @@ func (w *wan) scheduleAtTip() hotshot.Agenda {
 	return a
 }
 
-// missedBeacon returns node 0's metric espresso_beacon_output_missed, or -1 if it has none.
-func (w *wan) missedBeacon() float64 {
+// gauge returns a metric of node 0, or -1 if it has none.
+func (w *wan) gauge(name string) float64 {
 	families, err := w.nodes[0].Registry.Gather()
 	w.must(err)
 	for _, family := range families {
-		if family.GetName() == "espresso_beacon_output_missed" {
+		if family.GetName() == name {
 			return family.GetMetric()[0].GetGauge().GetValue()
 		}
 	}
@@ -67,7 +67,7 @@ func TestWideAreaNodeReportsAMissedBeaconBeforeProtocol6(t *testing.T) {
 			w.until("the next epoch", func() bool {
 				return w.nodes[0].Disk.Tip().Height > w.start.Params.First(types.Epoch(epoch))+2
 			})
-			if got := w.missedBeacon(); got != want {
+			if got := w.gauge("espresso_beacon_output_missed"); got != want {
 				t.Errorf("epoch %d: the metric is %v, want %v", epoch, got, want)
 			}
 		}

@@ -126,8 +126,8 @@ func (r *repeater) repeatAll() {
 	r.mu.Unlock()
 	for _, kind := range slices.Sorted(maps.Keys(messages)) {
 		// Nodes also write on timers, whose intervals are multiples of 5 seconds.
-		if past := time.Since(r.w.l1.StartedAt) % (5 * time.Second); past > 4500*time.Millisecond {
-			time.Sleep(time.Second)
+		for (time.Since(r.w.l1.StartedAt)+time.Second/2)%(5*time.Second) < time.Second {
+			time.Sleep(wanStep)
 		}
 		r.takeWrites()
 		before := r.w.totalUsage()
