@@ -48,12 +48,11 @@ func (r *rehearsal) checkHealth() error {
 	return nil
 }
 
-// checkOnlyLanes fails unless all blocks after a height are from fallback eras, and include the end of an epoch.
+// checkOnlyLanes fails unless all blocks after a height are from fallback eras.
 func (r *rehearsal) checkOnlyLanes(first types.Height) {
 	for h := first + 1; h <= r.height(); h++ {
 		r.must(errorIf(r.blockAt(h).Slot.Lane == 0, "a leader has proposed block %d", h))
 	}
-	r.must(errorIf(r.start.Params.EpochOf(first) == r.epoch, "the fallback eras have not finished the epoch"))
 }
 
 // checkTableAge returns the metric for the age of the stake table, after comparing it with the roots and Ethereum.

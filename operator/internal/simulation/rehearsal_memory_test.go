@@ -14,11 +14,12 @@ import (
 // memorySampleBytes is the mean distance between two samples of the heap profile.
 const memorySampleBytes = 32 << 10
 
-// slowCaches holds the caches that need more than four epochs to fill, each with its full size in bytes per node.
+// slowCaches holds the caches that can need more than four epochs to fill, each with its full size in bytes per node.
 var slowCaches = map[string]float64{
 	"txindex.(*recent).add":          (1 << 17) * 25,  // It is written to disk at txindex.recentLimit transactions.
 	"chain.(*headerCache).keep":      2048 * 900,      // See chain.maxHeaders.
 	"bls.(*PreparedKey).lines.func1": 7 * 15 * 18_000, // Seven epochs are open, and four keys form 15 sets.
+	"store.aligned":                  2 * 1_100_000,   // Two kinds of files each get a buffer on first use.
 }
 
 // memorySnapshot describes the whole process.

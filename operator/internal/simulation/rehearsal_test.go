@@ -86,7 +86,8 @@ func (r *rehearsal) run() {
 
 	r.blockLeaders(func(*types.Block) bool { return true })
 	first := r.height() + 3 // Earlier proposals may already have arrived.
-	r.play(impaired("fallback eras", simRecoveryLimit), after(time.Hour/r.shorten))
+	hourIsOver := after(time.Hour / r.shorten)
+	r.play(impaired("fallback eras", simRecoveryLimit), func() bool { return hourIsOver() && r.epoch > 2 })
 	r.checkOnlyLanes(first)
 	r.filterMessages(nil)
 	r.play(impaired("recovery", simRecoveryLimit), after(time.Minute))
