@@ -125,8 +125,9 @@ func (r *repeater) repeatAll() {
 	r.messages = map[string][]received{}
 	r.mu.Unlock()
 	for _, kind := range slices.Sorted(maps.Keys(messages)) {
-		// Nodes also write on timers, whose intervals are multiples of 5 seconds.
-		for (time.Since(r.w.l1.StartedAt)+time.Second/2)%(5*time.Second) < time.Second {
+		// Nodes also write on timers, whose intervals are multiples of 5 seconds. The one that saves the operator set
+		// starts with the first poll of Ethereum, which can take a second.
+		for (time.Since(r.w.l1.StartedAt)+time.Second/2)%(5*time.Second) < 2*time.Second {
 			time.Sleep(wanStep)
 		}
 		r.takeWrites()
