@@ -46,7 +46,7 @@ type durableSigner struct{ n *Node }
 // Sign implements soundness.Signer.
 func (s durableSigner) Sign(m types.Statement) (types.Signature, error) {
 	if a, ok := m.(types.Availability); ok { // This comes first, so that the sync covers the data that it finds.
-		if stored, err := s.stores(a); err != nil || !stored {
+		if stored, err := s.n.disk.HasIntactData(a.Epoch, a.Payload); err != nil || !stored {
 			return types.Signature{}, cmp.Or(err, errors.New("the payload is no longer stored"))
 		}
 	}
@@ -54,26 +54,4 @@ func (s durableSigner) Sign(m types.Statement) (types.Signature, error) {
 		return types.Signature{}, err
 	}
 	return s.n.signer.Sign(m)
-}
-
-// stores reports whether the node has a payload or its share. It reads those of blocks from before this start, because
-// their files may have been lost while the node was stopped. The store then drops them, and queues their repair.
-func (s durableSigner) stores(a types.Availability) (bool, error) {
-	disk := s.n.disk
-	b, err := disk.DecidedWith(a.Epoch, a.Payload)
-	if err != nil {
-		return false, err
-	}
-	if b == nil || b.Height > s.n.tip.Height {
-		return disk.HasData(a.Epoch, a.Payload)
-	}
-	data, err := disk.Payload(a.Epoch, a.Payload)
-	if data != nil || err != nil {
-		return data != nil, err
-	}
-	if damaged, err := disk.NeedsRepair(a.Epoch, a.Payload); damaged || err != nil {
-		return false, err
-	}
-	data, err = disk.Share(a.Epoch, a.Payload)
-	return data != nil, err
 }

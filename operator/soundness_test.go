@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
@@ -30,27 +29,26 @@ func TestNodeDoesNotSignForPayloadThatItLacks(t *testing.T) {
 }
 
 // The store only finds a lost file when it reads from it, which can be hours after a start.
-func TestNodeDoesNotSignForPayloadWhoseFileWasLostBeforeItsStart(t *testing.T) {
+func TestNodeDoesNotSignForPayloadInALostFileOfAnEarlierRun(t *testing.T) {
 	dir, a := t.TempDir(), types.Availability{Payload: types.Hash{1}}
-	disk, err := store.Open(dir, store.SmallOptions())
-	if err != nil {
+	open := func() *store.Store {
+		disk, err := store.Open(dir, store.SmallOptions())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return disk
+	}
+	disk := open()
+	if err := errors.Join(disk.PutPayload(a.Epoch, a.Payload, make([]byte, 100_000)), disk.Close()); err != nil {
 		t.Fatal(err)
 	}
+	disk = open()
 	defer disk.Close()
-	operatortest.DecideAcrossL1Jump(t, disk, 1)
-	tip, err := disk.BlockAt(disk.Tip().Height)
-	if err := errors.Join(err, disk.PutPayload(a.Epoch, a.Payload, make([]byte, 100_000))); err != nil {
-		t.Fatal(err)
-	}
-	signer := durableSigner{&Node{disk: disk, tip: tip}}
-	if stored, err := signer.stores(a); !stored {
-		t.Fatalf("the intact payload is not found: %v", err)
-	}
 	files, err := filepath.Glob(filepath.Join(dir, "*.bulk"))
 	if err != nil || len(files) != 1 || os.Remove(files[0]) != nil {
 		t.Fatalf("cannot remove the payload's file from %v: %v", files, err)
 	}
-	if stored, err := signer.stores(a); stored || err != nil {
-		t.Errorf("the lost payload counts as stored: %t, error: %v", stored, err)
+	if _, err := (durableSigner{&Node{disk: disk}}).Sign(a); err == nil {
+		t.Error("the node has signed")
 	}
 }

@@ -26,6 +26,11 @@ func (s *Store) putData(kind byte, e types.Epoch, commitment types.Hash, sync *p
 	if size > maxData {
 		return fmt.Errorf("store data of %s: %d bytes, limit %d", commitment, size, maxData)
 	}
+	if size > inline { // A lost copy must be dropped first, because setBulk does not replace it.
+		if _, err := s.hasIntact(kind, e, commitment); err != nil {
+			return fmt.Errorf("store data of %s: %w", commitment, err)
+		}
+	}
 	s.use.RLock()
 	defer s.use.RUnlock()
 	b, set := s.db.NewBatch(), setInline
