@@ -159,7 +159,7 @@ type Exchange struct {
 	certifier *availability.Certifier
 	making    chan struct{} // one token per uncertified batch of this node
 	missing   chan *types.AvailabilityCert
-	announced *lru.Cache[types.Hash, bool] // whether each recently accepted certificate was verified, by its hash
+	announced *lru.Cache[types.Hash, announcedCert] // by the hash of the certificate
 	watchers  []chan struct{}
 	freed     chan struct{} // signals that batches were finalized or the epoch changed
 
@@ -224,7 +224,7 @@ func New(cfg Config, operators int) (*Exchange, error) {
 	x := &Exchange{cfg: cfg, certifier: availability.NewCertifier(cfg.Domain, cfg.Crypto),
 		making: make(chan struct{}, cfg.Making), supplies: make(chan supplyRequest, committee.ExchangeUpTo),
 		missing: make(chan *types.AvailabilityCert, wanted), freed: make(chan struct{}, 1),
-		kept: map[types.Hash]types.Epoch{}, announced: lru.NewCache[types.Hash, bool](maxAnnounced)}
+		kept: map[types.Hash]types.Epoch{}, announced: lru.NewCache[types.Hash, announcedCert](maxAnnounced)}
 	x.authorBytes = max(cfg.Room/max(operators, 1), minAuthorBytes)
 	x.pool = batch.NewPool(batch.Limits{AuthorBytes: x.authorBytes, AuthorCount: authorCount, Decided: cfg.Decided,
 		Blocks: blocks})

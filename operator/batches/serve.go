@@ -92,6 +92,12 @@ func (ex *Exchange) refreshDecided(b *batch.Batch) error {
 // maxAnnounced is the number of certificates whose repetition a node recognizes after their batches are gone.
 const maxAnnounced = 1024
 
+// announcedCert is the state of a recently accepted certificate.
+type announcedCert struct {
+	verified bool
+	handled  bool // Its batch was here, or has been requested.
+}
+
 // receiveCertificate accepts an announced certificate. If the batch's author sent it, it is verified only when needed,
 // because the author can be penalized later. Otherwise it is verified immediately.
 func (ex *Exchange) receiveCertificate(from types.Address, encoded []byte) error {
@@ -105,8 +111,8 @@ func (ex *Exchange) receiveCertificate(from types.Address, encoded []byte) error
 	}
 	b, known := ex.get(cert.Payload)
 	id := types.Keccak(encoded)
-	verified, repeated := ex.announced.Get(id)
-	if known != nil || b == nil && repeated && !verified { // In the second case, the batch is no longer pending.
+	state, _ := ex.announced.Get(id)
+	if known != nil || b == nil && state.handled {
 		return nil
 	}
 	claim, err := ex.claim(com, cert)
@@ -115,23 +121,29 @@ func (ex *Exchange) receiveCertificate(from types.Address, encoded []byte) error
 	}
 	if author, ok := com.Index(from); b != nil && ok &&
 		b.Author == (batch.Author{Epoch: cert.Epoch, Operator: author}) {
-		ex.announced.Add(id, verified)
+		ex.announced.Add(id, announcedCert{verified: state.verified, handled: true})
 		return ex.storeCertificate(cert)
 	}
-	if !verified {
+	if !state.verified {
 		if err := ex.cfg.Crypto.Verify(claim); err != nil {
 			return fmt.Errorf("%w: %w", ErrOffence, err)
 		}
-		ex.announced.Add(id, true)
 	}
+	ex.announced.Add(id, announcedCert{verified: true, handled: true})
 	if b != nil {
 		return ex.storeCertificate(cert)
 	}
 	select {
 	case ex.missing <- cert:
 	default: // the queue is full, so the batch is fetched when a proposal refers to it
+		ex.noteNotFetched(cert)
 	}
 	return nil
+}
+
+// noteNotFetched lets the next announcement of a verified certificate request its batch again.
+func (ex *Exchange) noteNotFetched(cert *types.AvailabilityCert) {
+	ex.announced.Add(types.Keccak(batch.EncodeCertificate(cert)), announcedCert{verified: true})
 }
 
 func (ex *Exchange) get(digest types.Hash) (*batch.Batch, *types.AvailabilityCert) {
@@ -179,6 +191,7 @@ func (ex *Exchange) fetchMissing(ctx context.Context) error {
 			}
 			b, encoded, err := ex.fetch(ctx, cert.Epoch, cert.Payload, signers, false)
 			if err != nil {
+				ex.noteNotFetched(cert)
 				continue // no honest signer still has the batch, so its transactions must be final
 			}
 			var refusal *batch.Refusal

@@ -92,6 +92,8 @@ type storedShare struct {
 // storeOnce calls store, unless that has recently succeeded for the same receipt and the file is intact. A repeated
 // request then costs no write and no quota. It promises nothing new, because it gets the same signature.
 func (s *Service) storeOnce(id blob.ID, r blob.Receipt, share []byte, store func() error) error {
+	s.storing[id.Commitment[0]].Lock()
+	defer s.storing[id.Commitment[0]].Unlock()
 	if s.stored.Contains(storedShare{id, r}) {
 		if held, err := s.Store.Share(id); err == nil && bytes.Equal(held, share) {
 			return nil

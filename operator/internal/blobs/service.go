@@ -19,8 +19,10 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
+	"github.com/espresso-avs/espresso/operator/internal/verifyonce"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -75,6 +77,7 @@ type Service struct {
 	uploads   *semaphore.Weighted
 	signing   *semaphore.Weighted
 	stored    *lru.Cache[storedShare, struct{}] // See storeOnce.
+	storing   [256]disklock.Mutex               // Serializes storeOnce, by the first byte of the commitment.
 	warning   rate.Sometimes
 	health    health
 
@@ -99,6 +102,7 @@ type Service struct {
 
 // New returns a service. It signs no receipt before Run is called.
 func New(cfg Config) *Service {
+	cfg.Crypto = verifyonce.New(cfg.Crypto)
 	return &Service{
 		Config:      cfg,
 		metrics:     newMetrics(),

@@ -14,7 +14,9 @@ import (
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/operator/internal/capacity"
+	"github.com/espresso-avs/espresso/operator/internal/verifyonce"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -173,4 +175,25 @@ func TestFreeListsStayNearTheirShareOfASlowUplink(t *testing.T) {
 	if s.freeLists.AllowN(now, listBurst); idle != 8 || s.maxQueued(now) != 4 {
 		t.Errorf("%d namespaces may wait before a burst and %d after it, want 8 and 4", idle, s.maxQueued(now))
 	}
+}
+
+type rejectingCrypto struct{ verify.BLS }
+
+func (rejectingCrypto) Verify(...verify.Claim) error { return errors.New("checked again") }
+
+func TestRepeatedListCostsNoPairing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newChain(t, 1).service
+		com, _ := s.committee(0)
+		l, err := s.timestamp(t.Context(), 0, com, []*accepted{{data: []byte("x")}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for range 2 {
+			if _, err := s.serveList(t.Context(), p2p.Caller{}, append(make([]byte, 8), l.Encode(0)...)); err != nil {
+				t.Fatal(err)
+			}
+			s.cfg.Crypto.(*verifyonce.Crypto).Crypto = rejectingCrypto{}
+		}
+	})
 }

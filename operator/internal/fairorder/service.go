@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 	"github.com/espresso-avs/espresso/operator/internal/capacity"
 	"github.com/espresso-avs/espresso/operator/internal/places"
+	"github.com/espresso-avs/espresso/operator/internal/verifyonce"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -99,6 +100,7 @@ type Service struct {
 // New returns a Service. Call Handle, and then Run.
 func New(cfg Config) *Service {
 	cfg.MaxBytes = min(cfg.MaxBytes, fair.MaxListBytes)
+	cfg.Crypto = verifyonce.New(cfg.Crypto)
 	s := &Service{
 		cfg:        cfg,
 		wake:       make(chan struct{}, 1),
