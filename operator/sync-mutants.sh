@@ -58,7 +58,9 @@ go test -c -vet=off -overlay "$work/overlay.json" -o "$work/test" ./internal/sim
 status=0
 [ $# -eq 0 ] || names=("$@")
 for name in "${names[@]}"; do
-  MUTANT=$name TEST_SIZE=full "$work/test" -test.failfast -test.run '^TestWholeNodeSimulation$' >"$work/log" 2>&1 || true
+  for size in slow full; do # The short seeds find most mutants.
+    MUTANT=$name TEST_SIZE=$size "$work/test" -test.failfast -test.run '^TestWholeNodeSimulation$' >"$work/log" 2>&1 || break
+  done
   if found=$(grep -m 1 -E -o 'after .* (before that is durable|before its vault has that on disk)' "$work/log"); then
     echo "$name: found by $(grep -m 1 -E -o 'seed [0-9]+ failed' "$work/log" | cut -d' ' -f1,2) ${found:0:100}"
   else

@@ -62,7 +62,7 @@ func (c Config) readLink() link {
 }
 
 // outsideCommittee returns the limits of a node that creates no batches. Its uplink then does not show how fast its
-// transactions are ordered. Seed 454339436066 of TestWholeNodeSimulation fails without orderRate or behind.
+// transactions are ordered. The stored scenario join-during-overload-1 fails without orderRate or behind.
 func (l link) outsideCommittee(recent, connected bool) link {
 	l.orderRate, l.behind, l.cutOff = 0, !recent, !connected
 	return l

@@ -37,7 +37,7 @@ const (
 
 	rehearsalTxBytes  = 2000
 	rehearsalInterval = 200 * time.Millisecond // Between two transactions.
-	squaringTime      = 1610 * time.Nanosecond // See core/beacon/doc.go.
+	squaringTime      = 1610 * time.Nanosecond // 1.4 µs, plus 15% for the proof. See core/beacon/doc.go.
 	// slowBeaconSteps is the length of a VDF whose squarings wait in virtual time.
 	slowBeaconSteps = 2040
 )

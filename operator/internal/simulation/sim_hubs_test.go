@@ -41,6 +41,9 @@ func (g *simGenerator) chooseHubs() {
 		g.chooseNetworkThatLosesHubs()
 	}
 	g.final, g.faultsAt = operatortest.NewestProtocol, 20+r.IntN(60)
+	if g.Seed%3 == 0 { // Networks also select hubs without a later upgrade.
+		g.final = types.ProtocolHubs
+	}
 	g.Checkpoint, g.PrunedL1 = pickOne(r, 5, 20, 60), g.chance(70)
 	g.Network = fmt.Sprintf("n=%d,closed=%d,epoch=%d,protocol=%d,skew=%v,mbit=%v,far=%d", g.operators, g.closed,
 		g.epochBlocks, g.final, g.stakeSkew, g.mbit, r.IntN(2))

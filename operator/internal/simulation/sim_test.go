@@ -27,10 +27,10 @@ import (
 
 // The files sim_*_test.go are the randomized simulation of whole nodes, which docs/internals/simulation.md describes.
 
-// simQuickSeeds are short, and run for every change. Together, they have every kind of traffic, hubs, an upgrade, and a
-// crash in each of simRestoreStates.
+// simQuickSeeds are short, and run for every change. Together, they have every kind of traffic, hubs, an upgrade, a
+// new operator, and a crash in each of simRestoreStates.
 var simQuickSeeds = []uint64{1000000700001, 1000000700029, 1000000700050, 1000000700051, 1000000700052, 1000000700060,
-	1000000700015}
+	1000000700015, 1000000700056}
 
 // simFixedSeeds add long ones, and use every event together.
 var simFixedSeeds = slices.Concat(

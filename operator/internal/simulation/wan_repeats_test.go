@@ -25,11 +25,12 @@ func TestWideAreaRepeatedMessagesCostNoWriteAndNoPairing(t *testing.T) {
 	testsize.Slow(t)
 	t.Parallel()
 	const common = " full-certificate *types.HandOverMsg *types.AvailabilityMsg *types.TimeoutMsg *types.VoteMsg"
+	const certificateRequest = "request/batch-certificate"
 	const load = "epoch=40,cpu=1,kB=40,tx=20000,blobkB=20,blob=10000,readers=0,"
 	for name, c := range map[string]struct{ network, kinds string }{
 		"mesh":            {"n=5", "bulk batch piece request/blob-receipt request/dealing *types.CoinShareMsg *types.LaneDoneMsg"},
 		"hubs":            {"n=6,hubs=1,closed=2,entry=6", "bulk batch topic request/blob-receipt *types.GroupVotesMsg"},
-		"one-data-center": {"n=4,near=1,mbit=1000,kB=200,tx=200000", "request/push request/batch-certificate"},
+		"one-data-center": {"n=4,near=1,mbit=1000,kB=200,tx=200000", "request/push " + certificateRequest},
 	} {
 		t.Run(name, func(t *testing.T) {
 			runWAN(t, load+c.network, func(t *testing.T, w *wan) {
@@ -47,6 +48,10 @@ func TestWideAreaRepeatedMessagesCostNoWriteAndNoPairing(t *testing.T) {
 					t.Error("the fallback era had already ended")
 				}
 				w.loadUntil("the coin", func() bool { return !w.isInFallbackEra() })
+				if strings.Contains(c.kinds, certificateRequest) { // Authors only send it for a batch that stays pending.
+					r.blocksConsensus.Store(true)
+					w.loadUntil("a second announcement", func() bool { return r.has(certificateRequest) })
+				}
 				r.repeatAll()
 				for kind := range strings.FieldsSeq(c.kinds + common) {
 					if r.repeated[kind] == 0 {
@@ -60,10 +65,11 @@ func TestWideAreaRepeatedMessagesCostNoWriteAndNoPairing(t *testing.T) {
 
 // repeater records the messages that all nodes receive.
 type repeater struct {
-	w             *wan
-	paused        atomic.Bool // If set, the nodes receive nothing new.
-	blocksLeaders atomic.Bool
-	repeated      map[string]int
+	w               *wan
+	paused          atomic.Bool // If set, the nodes receive nothing new.
+	blocksLeaders   atomic.Bool
+	blocksConsensus atomic.Bool
+	repeated        map[string]int
 
 	mu       sync.Mutex // Guards the fields below.
 	messages map[string][]received
@@ -93,6 +99,9 @@ func (r *repeater) record(m received) bool {
 		return false
 	}
 	if m.kind == p2p.ClassConsensus.String() {
+		if r.blocksConsensus.Load() {
+			return false
+		}
 		message, _ := types.DecodeMessage(m.body) // Only the frames of full certificates have another format.
 		if m.kind = fmt.Sprintf("%T", message); fullcert.IsFrame(m.body) {
 			m.kind = "full-certificate"
@@ -102,6 +111,12 @@ func (r *repeater) record(m received) bool {
 	defer r.mu.Unlock()
 	r.messages[m.kind] = append(r.messages[m.kind], m)
 	return true
+}
+
+func (r *repeater) has(kind string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.messages[kind]) > 0
 }
 
 // takeWrites makes the stores durable, and returns the files that were synced since the last call.
