@@ -192,11 +192,14 @@ func (ex *Exchange) fetchMissing(ctx context.Context) error {
 			b, encoded, err := ex.fetch(ctx, cert.Epoch, cert.Payload, signers, false)
 			if err != nil {
 				ex.noteNotFetched(cert)
-				continue // no honest signer still has the batch, so its transactions must be final
+				continue // Its transactions are final, or its signers are unreachable.
 			}
 			var refusal *batch.Refusal
 			if err := ex.admit(cert.Payload, b, encoded); err != nil && !errors.As(err, &refusal) {
 				return err
+			}
+			if refusal != nil && refusal.Reason == batch.AuthorFull {
+				ex.noteNotFetched(cert)
 			}
 			if err := ex.storeCertificate(cert); err != nil {
 				return err

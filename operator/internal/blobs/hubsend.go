@@ -146,7 +146,7 @@ func (s *Service) askHub(ctx context.Context, com *committee.Committee, d disper
 }
 
 func (s *Service) verifySum(com *committee.Committee, r blob.Receipt, signers types.Bitmap, sig types.Signature) error {
-	return s.Crypto.Verify(verify.Claim{Committee: com, Signers: signers, Digest: types.Digest(s.Separator, r),
+	return s.sums.Verify(verify.Claim{Committee: com, Signers: signers, Digest: types.Digest(s.Separator, r),
 		Sig: sig})
 }
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
-	"github.com/espresso-avs/espresso/operator/internal/verifyonce"
 )
 
 func TestRequestThatIsRepeatedDuringItsWriteIsStoredOnce(t *testing.T) {
@@ -44,7 +43,7 @@ func TestRepeatedGroupRequestCostsNoPairing(t *testing.T) {
 		var again atomic.Pointer[func()]
 		checks := &countingCrypto{}
 		for i, hub := range c.nodes[:clusterHubs] {
-			hub.Crypto.(*verifyonce.Crypto).Crypto = checks
+			hub.Crypto, hub.sums.Crypto = checks, checks
 			c.replaced[i][groupProtocol(false).Name] = func(ctx context.Context, from types.Address,
 				body []byte) ([]byte, error) {
 				f := func() { _, _ = hub.Pass(c.t.Context(), from, body, false) }

@@ -92,6 +92,7 @@ type Service struct {
 	failedHubs   suspects                     // They have not returned a valid sum of receipts.
 	forgers      suspects                     // They have sent this hub an invalid receipt.
 	wrongListers suspects                     // They have sent this leaf a wrong list.
+	sums         *verifyonce.Crypto           // Verifies sums of receipts.
 	lists        listCache
 
 	mu     sync.Mutex // Guards the fields below.
@@ -102,7 +103,6 @@ type Service struct {
 
 // New returns a service. It signs no receipt before Run is called.
 func New(cfg Config) *Service {
-	cfg.Crypto = verifyonce.New(cfg.Crypto)
 	return &Service{
 		Config:      cfg,
 		metrics:     newMetrics(),
@@ -117,6 +117,7 @@ func New(cfg Config) *Service {
 		reads:       make(chan blobRead, maxQueuedReads),
 		arrivalTime: arrivalTime,
 		references:  map[types.Height]map[blob.ID]int{},
+		sums:        verifyonce.New(cfg.Crypto),
 		passed:      map[passKey]int{},
 		groupSlots: map[bool]*semaphore.Weighted{
 			false: semaphore.NewWeighted(groupRequests),

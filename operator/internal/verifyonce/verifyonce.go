@@ -10,8 +10,8 @@ import (
 
 const rememberedChecks = 1024
 
-// Crypto wraps a signature scheme. It identifies a committee by its epoch, so all committees must come from one chain.
-// It is safe for concurrent use.
+// Crypto wraps a signature scheme. It identifies a committee by its epoch, so it is only for the stake tables of one
+// chain, and not for DA committees. It is safe for concurrent use.
 type Crypto struct {
 	verify.Crypto
 	valid *lru.Cache[types.Hash, struct{}]
