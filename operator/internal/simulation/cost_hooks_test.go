@@ -44,7 +44,8 @@ func (c meteredCrypto) Verify(claims ...verify.Claim) error {
 	work := usage{CPU: time.Duration(costs.Check - costs.More), Checks: len(claims)}
 	for i, claim := range claims {
 		if slices.ContainsFunc(claims[:i], func(other verify.Claim) bool {
-			return other.Digest == claim.Digest && len(claims) >= mergeFrom || slices.Equal(other.Signers, claim.Signers)
+			return other.Digest == claim.Digest && len(claims) >= mergeFrom ||
+				slices.Equal(other.Signers, claim.Signers)
 		}) {
 			work.CPU += mergedCost
 		} else {

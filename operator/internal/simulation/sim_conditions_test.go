@@ -37,8 +37,8 @@ func (g *simGenerator) addConditions() {
 		g.Beacon = 5 + g.IntN(40)
 	}
 	if g.hasEpochs() && g.chance(50) {
-		g.add(simEvent{At: g.IntN(g.faultsEnd), Do: "fallback", Offset: g.IntN(9) - 3, Eras: pickOne(g.Rand, 1, 1, 2, 5),
-			Alone: g.chance(30)})
+		g.add(simEvent{At: g.IntN(g.faultsEnd), Do: "fallback", Offset: g.IntN(9) - 3,
+			Eras: pickOne(g.Rand, 1, 1, 2, 5), Alone: g.chance(30)})
 	}
 	g.addRestoreCrashes()
 }

@@ -62,9 +62,10 @@ func (s *sim) newestEra() (newest types.Rank) {
 // operators and Ethereum work.
 func (s *sim) checkRenewal(b *simBlock) {
 	if b.Height != s.start.Params.Root(b.Slot.Epoch) || b.Slot.Era == 0 || b.Slot.Era > 2*simRenewalEras ||
-		time.Since(s.ethereumImpaired) < simRecoveryLimit || slices.ContainsFunc(s.operators, func(o *simOperator) bool {
-		return time.Since(o.voting.fault) < simDeliveryLimit
-	}) {
+		time.Since(s.ethereumImpaired) < simRecoveryLimit ||
+		slices.ContainsFunc(s.operators, func(o *simOperator) bool {
+			return time.Since(o.voting.fault) < simDeliveryLimit
+		}) {
 		return
 	}
 	if s.counts["checked roots after a fallback era"]++; b.Header.NextTable.IsZero() {

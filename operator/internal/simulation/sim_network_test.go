@@ -108,7 +108,8 @@ func nodeLog(i int) zerolog.Logger {
 func (s *simNetwork) openNode(ctx context.Context, i int, cfg operator.Config, l1 *chain.Chain,
 	deps operator.Dependencies) (*operator.Node, error) {
 	s.must(l1.Resume(filepath.Join(cfg.DataDir, "l1.position")))
-	genesis, err := daemon.AwaitStart(ctx, l1, s.ethereum.deployment, deps.Log, filepath.Join(cfg.DataDir, "genesis.json"))
+	genesis, err := daemon.AwaitStart(ctx, l1, s.ethereum.deployment, deps.Log,
+		filepath.Join(cfg.DataDir, "genesis.json"))
 	if err != nil {
 		return nil, err
 	}

@@ -71,7 +71,8 @@ func TestWideAreaFallbackEraOf200OperatorsTakesAtMost10Seconds(t *testing.T) {
 			}
 		}
 		t.Logf("the era took %v, and its elected lane has %d kB; per node: %d writes of the safety record, %d checks "+
-			"and %v of unscaled CPU time", took, laneBytes/1000, used.Records/n, used.Checks/n, used.CPU/time.Duration(n))
+			"and %v of unscaled CPU time", took, laneBytes/1000, used.Records/n, used.Checks/n,
+			used.CPU/time.Duration(n))
 		if took > 10*time.Second || used.Records/n > 2*n || laneBytes < 50_000 {
 			t.Error("want at most 10 s and two writes per lane, for a lane of at least 50 kB")
 		}
@@ -128,7 +129,8 @@ func (w *wan) checkRecovery(limit time.Duration) {
 	for i, view := range w.views {
 		w.loadUntil("a healthy node", func() bool {
 			w.collectSamples()
-			return view.Tip() > height+8 && w.status(i).Rank.Era.Steady() && len((&simProcess{view: view}).problems()) == 0
+			return view.Tip() > height+8 && w.status(i).Rank.Era.Steady() &&
+				len((&simProcess{view: view}).problems()) == 0
 		})
 	}
 	took := time.Since(began)

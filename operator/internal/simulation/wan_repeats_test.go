@@ -28,7 +28,8 @@ func TestWideAreaRepeatedMessagesCostNoWriteAndNoPairing(t *testing.T) {
 	const certificateRequest = "request/batch-certificate"
 	const load = "epoch=40,cpu=1,kB=40,tx=20000,blobkB=20,blob=10000,readers=0,"
 	for name, c := range map[string]struct{ network, kinds string }{
-		"mesh":            {"n=5", "bulk batch piece request/blob-receipt request/dealing *types.CoinShareMsg *types.LaneDoneMsg"},
+		"mesh": {"n=5",
+			"bulk batch piece request/blob-receipt request/dealing *types.CoinShareMsg *types.LaneDoneMsg"},
 		"hubs":            {"n=6,hubs=1,closed=2,entry=6", "bulk batch topic request/blob-receipt *types.GroupVotesMsg"},
 		"one-data-center": {"n=4,near=1,mbit=1000,kB=200,tx=200000", "request/push " + certificateRequest},
 	} {
@@ -48,7 +49,7 @@ func TestWideAreaRepeatedMessagesCostNoWriteAndNoPairing(t *testing.T) {
 					t.Error("the fallback era had already ended")
 				}
 				w.loadUntil("the coin", func() bool { return !w.isInFallbackEra() })
-				if strings.Contains(c.kinds, certificateRequest) { // Authors only send it for a batch that stays pending.
+				if strings.Contains(c.kinds, certificateRequest) { // Authors only send it if a batch stays pending.
 					r.blocksConsensus.Store(true)
 					w.loadUntil("a second announcement", func() bool { return r.has(certificateRequest) })
 				}
