@@ -30,7 +30,8 @@ func TestWideAreaRepeatedMessagesCostNoWriteAndNoPairing(t *testing.T) {
 	for name, c := range map[string]struct{ network, kinds string }{
 		"mesh": {"n=5",
 			"bulk batch piece request/blob-receipt request/dealing *types.CoinShareMsg *types.LaneDoneMsg"},
-		"hubs":            {"n=6,hubs=1,closed=2,entry=6", "bulk batch topic request/blob-receipt *types.GroupVotesMsg"},
+		"hubs": {"n=6,hubs=1,closed=2,entry=6",
+			"bulk batch topic request/blob-receipt *types.GroupVotesMsg"},
 		"one-data-center": {"n=4,near=1,mbit=1000,kB=200,tx=200000", "request/push " + certificateRequest},
 	} {
 		t.Run(name, func(t *testing.T) {
