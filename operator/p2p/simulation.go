@@ -47,7 +47,9 @@ func (c *Config) interceptMessages() {
 	}
 	frames, gossip := c.Handler, c.Gossip
 	c.Handler = func(ctx context.Context, from types.Address, class Class, body []byte) error {
-		return pass(ctx, class.String(), body, func(ctx context.Context) error { return frames(ctx, from, class, body) })
+		return pass(ctx, class.String(), body, func(ctx context.Context) error {
+			return frames(ctx, from, class, body)
+		})
 	}
 	if gossip != nil {
 		c.Gossip = func(ctx context.Context, from types.Address, topic string, body []byte) error {
