@@ -37,3 +37,23 @@ type OutsiderRanker interface {
 	// OutsidersBefore returns the number of outsiders that precede this node, in an order that all of them share.
 	OutsidersBefore(types.Epoch) int
 }
+
+// Interceptor is a p2p.Simulation that can drop or repeat what a node receives.
+type Interceptor interface {
+	// Intercept is called instead of the handler of a frame, a gossip message or a request. The kind is the name of its
+	// class or protocol. A frame's or message's handler returns no response.
+	Intercept(ctx context.Context, kind string, body []byte, handle Handler) ([]byte, error)
+}
+
+// Handler passes an intercepted message to its node.
+type Handler func(context.Context) ([]byte, error)
+
+// InterceptFunc makes a simulation that embeds it an Interceptor.
+type InterceptFunc func(ctx context.Context, kind string, body []byte, handle Handler) ([]byte, error)
+
+var _ Interceptor = InterceptFunc(nil)
+
+// Intercept calls f.
+func (f InterceptFunc) Intercept(ctx context.Context, kind string, body []byte, handle Handler) ([]byte, error) {
+	return f(ctx, kind, body, handle)
+}

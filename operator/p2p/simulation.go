@@ -16,6 +16,7 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/optional"
 )
 
 // Simulation replaces the operating system's TCP sockets in tests and benchmarks. Streams, admission, queues and limits
@@ -27,17 +28,9 @@ type Simulation interface {
 	Security(crypto.PrivKey) sec.SecureTransport
 }
 
-// interceptor is a Simulation that can drop or repeat what a node receives.
-type interceptor interface {
-	// Intercept is called instead of the handler of a frame, a gossip message or a request. The kind is the name of its
-	// class or protocol. A frame's or message's handler returns no response.
-	Intercept(ctx context.Context, kind string, body []byte,
-		handle func(context.Context) ([]byte, error)) ([]byte, error)
-}
-
 // interceptMessages passes frames and gossip messages through the simulation, if that is an interceptor.
 func (c *Config) interceptMessages() {
-	in, ok := c.Simulation.(interceptor)
+	in, ok := c.Simulation.(optional.Interceptor)
 	if !ok {
 		return
 	}
@@ -60,7 +53,7 @@ func (c *Config) interceptMessages() {
 
 // interceptRequests is like interceptMessages, for the handler of one protocol.
 func (c *Config) interceptRequests(protocol string, serve Serve) Serve {
-	in, ok := c.Simulation.(interceptor)
+	in, ok := c.Simulation.(optional.Interceptor)
 	if !ok {
 		return serve
 	}

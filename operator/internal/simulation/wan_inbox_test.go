@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/optional"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
@@ -14,7 +15,7 @@ import (
 type received struct {
 	kind   string
 	body   []byte
-	handle func(context.Context) ([]byte, error) // Passes it to the node.
+	handle optional.Handler
 }
 
 // inbox decides which messages one node receives. The zero value passes all of them.
@@ -31,12 +32,10 @@ func (w *wan) filterMessages(passes func(received) bool) {
 
 type interceptedNetwork struct {
 	p2p.Simulation
-	*inbox
+	optional.InterceptFunc
 }
 
-// Intercept is called by package p2p.
-func (in *inbox) Intercept(ctx context.Context, kind string, body []byte,
-	handle func(context.Context) ([]byte, error)) ([]byte, error) {
+func (in *inbox) intercept(ctx context.Context, kind string, body []byte, handle optional.Handler) ([]byte, error) {
 	switch passes := in.passes.Load(); {
 	case passes == nil || *passes == nil || (*passes)(received{kind, body, handle}):
 		return handle(ctx)

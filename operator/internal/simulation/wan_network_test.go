@@ -272,7 +272,7 @@ func (w *wan) wrapHooks(i int, hooks *inspect.Hooks) {
 	if !w.setup.isFree() {
 		w.machines[i].meter(hooks)
 	}
-	hooks.Network = interceptedNetwork{hooks.Network, w.inboxes[i]}
+	hooks.Network = interceptedNetwork{hooks.Network, w.inboxes[i].intercept}
 }
 
 func (w *wan) stop(i int) {
